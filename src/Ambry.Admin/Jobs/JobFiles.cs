@@ -63,7 +63,7 @@ internal sealed class JobFiles(IDisk disk, ILogger logger)
             await disk.WriteAtomicAsync(PathOf(record.Id), (byte[])[.. HeaderOf(json), .. json], default);
             return true;
         }
-        catch (IOException fault)
+        catch (Exception fault) when (fault is IOException or InsufficientMemoryException)
         {
             Log.JobNotStored(logger, record.Id, fault.Message);
             if (record is { End: not null } or { Epoch: null })
@@ -86,7 +86,7 @@ internal sealed class JobFiles(IDisk disk, ILogger logger)
         {
             disk.Delete(PathOf(id));
         }
-        catch (IOException fault)
+        catch (Exception fault) when (fault is IOException or InsufficientMemoryException)
         {
             Log.JobNotStored(logger, id, fault.Message);
         }
@@ -116,7 +116,8 @@ internal sealed class JobFiles(IDisk disk, ILogger logger)
                 ? record
                 : throw new InvalidDataException("it is damaged, or of another version");
         }
-        catch (Exception fault) when (fault is IOException or InvalidDataException or JsonException)
+        catch (Exception fault) when (fault is IOException or InvalidDataException or JsonException
+            && !DiskException.IsProcessLimit(fault))
         {
             Log.JobFileIgnored(logger, PathOf(name), fault.Message);
             return null;

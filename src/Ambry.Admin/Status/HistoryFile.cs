@@ -69,7 +69,8 @@ internal sealed class HistoryFile(IDisk disk, ILogger logger) : IAsyncDisposable
         }
     }
 
-    public async ValueTask DisposeAsync() => await (_rings is not null ? WriteAsync() : Task.CompletedTask);
+    public async ValueTask DisposeAsync() =>
+        await (_rings is { IsFaulted: false } ? WriteAsync() : Task.CompletedTask);
 
     private async Task<HistoryRings> ReadAsync()
     {
@@ -77,7 +78,8 @@ internal sealed class HistoryFile(IDisk disk, ILogger logger) : IAsyncDisposable
         {
             return new HistoryRings(await disk.TryReadAllAsync(Name, HistoryRings.SizeBytes, CancellationToken.None));
         }
-        catch (Exception fault) when (fault is IOException or InvalidDataException or UnauthorizedAccessException)
+        catch (Exception fault) when (fault is IOException or InvalidDataException or UnauthorizedAccessException
+            && !DiskException.IsProcessLimit(fault))
         {
             Log.HistoryUnavailable(logger, "read", fault.Message);
             return new HistoryRings(null);

@@ -1,6 +1,7 @@
 using Ambry.Admin.Api;
 using Ambry.Admin.Metrics;
 using Ambry.Admin.Status;
+using Ambry.Integration.Tests.Support;
 using Ambry.Testing;
 
 namespace Ambry.Integration.Tests.Admin;
@@ -99,13 +100,16 @@ public sealed class HistoryTests
         (await RunAsync(Noon)).ShouldBe([2]);
     }
 
-    [Fact]
-    public async Task A_read_that_failed_for_lack_of_a_thread_is_repeated()
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_read_that_met_a_limit_of_the_process_is_repeated(bool isOfThreads)
     {
         await RunAsync(Noon);
         await using var file = new HistoryFile(_disk, _log);
-        _disk.ReadFault = _ => throw new InsufficientMemoryException();
-        await Should.ThrowAsync<InsufficientMemoryException>(file.WriteAsync);
+        Exception limit = isOfThreads ? new InsufficientMemoryException() : ProcessLimits.TooManyOpenFiles();
+        _disk.ReadFault = _ => throw limit;
+        await Should.ThrowAsync(file.WriteAsync, limit.GetType());
         _disk.ReadFault = null;
 
         (await file.OpenAsync(default)).ToReport(Noon, Minutes).Points.ShouldHaveSingleItem().Requests.ShouldBe(1);

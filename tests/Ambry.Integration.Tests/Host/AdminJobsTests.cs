@@ -1,4 +1,5 @@
 using Ambry.Admin.Jobs;
+using Ambry.Integration.Tests.Support;
 using Ambry.Protocol;
 using Ambry.Testing;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -220,6 +221,28 @@ public sealed class AdminJobsTests : IAsyncLifetime, IJobHost
         left.WriteFault = _disk.WriteFault;
         await RestartAsync(left);
         await ShouldBeInterruptedAsync("its record cannot be stored");
+    }
+
+    [Fact]
+    public async Task A_job_ends_although_its_disk_gets_no_thread()
+    {
+        _disk.WriteFault = _ => throw new InsufficientMemoryException();
+
+        AdminJob job = await StartAsync((_, _) => Task.FromResult(new JobResult(IsClean: true, "")));
+
+        (await EndOfAsync(job)).Outcome.ShouldBe(JobOutcome.Done);
+    }
+
+    [Fact]
+    public async Task A_record_outlasts_a_start_with_too_many_open_files()
+    {
+        string id = (await StartStepsAsync()).Id;
+        SimDisk left = _disk.Copy();
+        left.ReadFault = _ => ProcessLimits.TooManyOpenFiles();
+
+        await RestartAsync(left);
+
+        left.ListFiles("admin_jobs").ShouldBe([id]);
     }
 
     [Fact]
