@@ -21,6 +21,7 @@ internal sealed class JobFiles(IDisk disk, ILogger logger)
     private readonly SemaphoreSlim _gate = new(1, 1);
 
     /// <summary>Returns the intact records, and deletes the damaged ones.</summary>
+    /// <exception cref="IOException">The process is at a limit. A skipped job could resume much later.</exception>
     public async Task<List<JobRecord>> ReadAllAsync(CancellationToken token)
     {
         var records = new List<JobRecord>();
@@ -38,7 +39,7 @@ internal sealed class JobFiles(IDisk disk, ILogger logger)
                 }
             }
         }
-        catch (IOException fault)
+        catch (IOException fault) when (!DiskException.IsProcessLimit(fault))
         {
             Log.JobFileIgnored(logger, Folder, fault.Message);
         }

@@ -234,13 +234,13 @@ public sealed class AdminJobsTests : IAsyncLifetime, IJobHost
     }
 
     [Fact]
-    public async Task A_record_outlasts_a_start_with_too_many_open_files()
+    public async Task A_start_with_too_many_open_files_fails_and_keeps_the_records()
     {
         string id = (await StartStepsAsync()).Id;
         SimDisk left = _disk.Copy();
         left.ReadFault = _ => ProcessLimits.TooManyOpenFiles();
 
-        await RestartAsync(left);
+        await Should.ThrowAsync<IOException>(() => RestartAsync(left));
 
         left.ListFiles("admin_jobs").ShouldBe([id]);
     }
