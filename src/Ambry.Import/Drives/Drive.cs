@@ -24,7 +24,8 @@ internal sealed record Drive(PlainFolder Files, string Deployment, string Id, st
 
     /// <summary>Whether an exception means that one drive cannot supply something.</summary>
     public static bool IsFault(Exception fault) => Packed.IsMalformed(fault)
-        || fault is JsonException or UnauthorizedAccessException or (IOException and not SourceException);
+        || (fault is JsonException or UnauthorizedAccessException or (IOException and not SourceException)
+            && !DiskException.IsProcessLimit(fault));
 
     /// <summary>Returns null, and the predicate of a sentence, for a folder that is no usable drive.</summary>
     public static Drive? TryOpen(string path, out string fault)

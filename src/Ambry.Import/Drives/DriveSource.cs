@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using Ambry.Disks;
 using Ambry.Import.Sources;
 using Ambry.Metadata;
 
@@ -171,8 +172,15 @@ internal sealed class DriveSource : IImportSource
     private Task<T> RunAsync<T>(Func<T> read, CancellationToken token) => Task.Run(
         () =>
         {
-            RequireStopped();
-            return read();
+            try
+            {
+                RequireStopped();
+                return read();
+            }
+            catch (IOException fault) when (DiskException.IsProcessLimit(fault))
+            {
+                throw new SourceException(SourceFault.Unavailable, fault.Message);
+            }
         },
         token);
 }
