@@ -160,7 +160,9 @@ def the_rest_is_refused_and_named_until_it_is_replaced():
     with moved.misread(frees=True) as wrong:
         pass
     with moved.run(os.environ["AMBRY"]) as ambry:
-        until(lambda: (lines := moved.findings()) and "so far" not in str(lines), "the check ends", pause=1)
+        # The first pass can meet a store that is still starting, and leaves those keys to the second.
+        until(lambda: (lines := moved.findings())[1:] and all("no order of its fragments fits" in line for line in lines[1:])
+              and "so far" not in lines[0], lambda: f"the check ends: {moved.findings()}", pause=1)
         refused = moved.refused()
         print(f"# six drives: {len(refused)} keys stay wrong", flush=True)
         assert 0 < len(refused) < len(wrong) and len(moved.findings()) == len(refused) + 1
