@@ -13,20 +13,6 @@ internal sealed class FailedEvents(FeedServices services, TargetDefinition targe
     : FailedItems(services, target, query)
 {
     private readonly DeadLetters _letters = new(services, target);
-    private readonly WorkerWaits _workers = new(services, target.Name);
-
-    public override async Task<(IReadOnlyList<FailedItem> Items, FailureCursor? Next)> RunAsync(
-        FailureCursor cursor, CancellationToken token)
-    {
-        if (Query.Action == FailureAction.Skip && cursor == new FailureCursor(Shard: 0))
-        {
-            await _workers.AwaitStoredAsync(token);
-        }
-
-        var page = await base.RunAsync(cursor, token);
-        await _workers.AwaitRestartsAsync(token);
-        return page;
-    }
 
     protected override async Task VisitQueuedAsync(int shard, QueuedFailure[] queued, CancellationToken token)
     {
@@ -39,7 +25,7 @@ internal sealed class FailedEvents(FeedServices services, TargetDefinition targe
                 (each, reader) =>
                     each == shard ? QueueNote.Of(reader).Without(sequences).AddTo(default).ToArray() : null,
                 token);
-            await _workers.NoteChangeAsync(shard, token);
+            await Workers.NoteChangeAsync(shard, token);
         }
 
         foreach (var (bucket, key, entry, record) in queued.Where(one => !one.Entry.IsRecorded))
@@ -51,7 +37,6 @@ internal sealed class FailedEvents(FeedServices services, TargetDefinition targe
 
     protected override async Task<FailureCursor?> VisitSetAsideAsync(FailureCursor cursor, CancellationToken token)
     {
-        await _workers.AwaitRestartsAsync(token);
         await using var connection = new EventConnection(Services, Target);
         var (names, isTruncated) = await _letters.ListAsync(cursor.Key, PageItems, token);
         foreach (string name in names)

@@ -25,6 +25,8 @@ internal abstract class FailedItems(FeedServices services, TargetDefinition targ
 
     protected FailureQuery Query => query;
 
+    protected WorkerWaits Workers { get; } = new(services, target.Name);
+
     protected bool IsPageFull => _items.Count >= PageItems || services.Time.GetElapsedTime(_began) >= PageTime;
 
     public static FailedItems Of(FeedServices services, TargetDefinition target, FailureQuery query) =>
@@ -33,26 +35,32 @@ internal abstract class FailedItems(FeedServices services, TargetDefinition targ
             : new FailedEvents(services, target, query);
 
     /// <returns>Also where to go on; null after the last page.</returns>
-    public virtual async Task<(IReadOnlyList<FailedItem> Items, FailureCursor? Next)> RunAsync(
+    public async Task<(IReadOnlyList<FailedItem> Items, FailureCursor? Next)> RunAsync(
         FailureCursor cursor, CancellationToken token)
     {
+        if (query.Action == FailureAction.Skip && cursor == new FailureCursor(Shard: 0))
+        {
+            await Workers.AwaitStoredAsync(token);
+        }
+
         FailureCursor? next = cursor;
         _began = services.Time.GetTimestamp();
         await services.Feed.CatchUpAsync(token);
         do
         {
-            next = await (next.Shard < services.Feed.ShardCount
-                ? VisitQueueAsync(next, token)
-                : VisitSetAsideAsync(next, token));
+            bool isOfQueue = next.Shard < services.Feed.ShardCount;
+            await (isOfQueue ? Task.CompletedTask : Workers.AwaitRestartsAsync(token));
+            next = await (isOfQueue ? VisitQueueAsync(next, token) : VisitSetAsideAsync(next, token));
         }
         while (next is not null && !IsPageFull);
+        await Workers.AwaitRestartsAsync(token);
         return (_items, next);
     }
 
     protected void Add(FailedItem item)
     {
         _items.Add(item);
-        if (query.Action == FailureAction.Skip)
+        if (item.State == ItemState.Skipped)
         {
             services.Metrics.Attempted(target.Name, "skipped");
             Log.ItemSkipped(services.Audit, $"{item.Bucket}/{item.Key}", target.Name);

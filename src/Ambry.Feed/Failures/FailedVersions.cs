@@ -113,6 +113,7 @@ internal sealed class FailedVersions(FeedServices services, TargetDefinition tar
                 (each, reader) =>
                     each == shard ? QueueNote.Of(reader).Without(sequences).AddTo(reader.Note).ToArray() : null,
                 token);
+            await Workers.NoteChangeAsync(shard, token);
         }
 
         foreach (var (bucket, key, entry, record) in queued.Where(one => !one.Entry.IsRecorded))
@@ -131,16 +132,23 @@ internal sealed class FailedVersions(FeedServices services, TargetDefinition tar
             if (await letters.ReadAsync(name, token) is { } letter && Query.Matches(letter.Bucket, letter.Key)
                 && VersionChangeItem.TryParse(letter) is { Version: not null } change)
             {
-                string? cause = Query.Action == FailureAction.Retry ? await ResendAsync(change, token) : letter.Reason;
-                ItemState state = Query.Action == FailureAction.Skip ? ItemState.Skipped
-                    : cause is null ? ItemState.Delivered
-                    : ItemState.SetAside;
+                var (state, cause) = Query.Action switch
+                {
+                    FailureAction.Retry => await ResendAsync(change, token) is { } failure
+                        ? (ItemState.SetAside, failure)
+                        : (ItemState.Delivered, letter.Reason),
+                    FailureAction.Skip when change.Kind == VersionChangeKind.Deletion
+                        && await Workers.MayRepeatAsync(change.Shard, change.Sequence, token) =>
+                        (ItemState.SetAside, "it is still in the target's backlog; skip it again when that has gone"),
+                    FailureAction.Skip => (ItemState.Skipped, letter.Reason),
+                    _ => (ItemState.SetAside, letter.Reason),
+                };
                 if (state != ItemState.SetAside)
                 {
                     await letters.RemoveAsync(name, token);
                 }
 
-                Add(new(letter.Bucket, letter.Key, change.Version.Id, state, cause ?? letter.Reason));
+                Add(new(letter.Bucket, letter.Key, change.Version.Id, state, cause));
             }
 
             cursor = cursor with { Key = name };

@@ -15,6 +15,28 @@ internal sealed class WorkerWaits(FeedServices services, string target)
     // The generation that a change gave the reader of each shard. The next worker's claim replaces it.
     private readonly Dictionary<int, ulong?> _changed = [];
 
+    // For each shard, tells the sequences that its stored reader has not finished.
+    private readonly Dictionary<int, Func<ulong, bool>> _unfinished = [];
+
+    /// <summary>
+    /// Whether a worker will meet a record again, as after a crash. It reads each shard's reader once, and an old
+    /// answer errs only towards true.
+    /// </summary>
+    public async Task<bool> MayRepeatAsync(int shard, ulong sequence, CancellationToken token)
+    {
+        if (!_unfinished.ContainsKey(shard) && shard >= 0 && shard < services.Feed.ShardCount
+            && await services.Feed.Readers.FindAsync(shard, target, token) is { } reader)
+        {
+            var note = QueueNote.Of(reader);
+            var queued = note.ListEntries().Select(entry => entry.Sequence).ToHashSet();
+            _unfinished[shard] = one => one > note.Read.Sequence || queued.Contains(one);
+        }
+
+        // A letter from before a restore, or from another site, may name a record that this feed lacks.
+        return _unfinished.GetValueOrDefault(shard)?.Invoke(sequence) == true
+            && sequence <= (await services.Feed.GetHeadAsync(token)).Positions[shard].Sequence;
+    }
+
     /// <summary>Waits until the stored queues show the outcome of a first attempt at each record so far.</summary>
     public async Task AwaitStoredAsync(CancellationToken token)
     {

@@ -1,5 +1,6 @@
 using Amazon.S3.Model;
 using Ambry.Feed.Delivery;
+using Ambry.Feed.Failures;
 using Ambry.Integration.Tests.Support;
 using Ambry.Testing;
 
@@ -138,6 +139,24 @@ public sealed class ReplicatedDeletionTests(FeedStores stores) : IAsyncLifetime,
         (await FeedStores.ControlAsync(stores.Here, 0, "replication", "status", _pair.Name)).ShouldContain("1 pending");
         _pair.Relay.LosesAnswer = () => false;
         await Poll.UntilAsync(async () => await _pair.ListAsync(stores.There, "a") is [], Poll.Limit, "a copy stays");
+    }
+
+    [Fact]
+    public async Task A_deletion_is_not_skipped_while_a_worker_would_meet_it_again()
+    {
+        string id = await _pair.PutAsync("a", "1");
+        await SendAsync("a");
+        await _pair.StoreReaderAsync("a");
+        await _pair.DeleteAsync("a", id);
+        TargetItem deletion = (await _pair.ReadAsync("a")).ShouldHaveSingleItem();
+        deletion.Cause = "refused";
+        await deletion.RecordFailureAsync(default);
+
+        (await _pair.SkipAllAsync()).ShouldHaveSingleItem().State.ShouldBe(ItemState.SetAside);
+
+        await _pair.StoreReaderAsync("a");
+        (await _pair.SkipAllAsync()).ShouldHaveSingleItem().State.ShouldBe(ItemState.Skipped);
+        (await _pair.SkipAllAsync()).ShouldBeEmpty();
     }
 
     [Fact]

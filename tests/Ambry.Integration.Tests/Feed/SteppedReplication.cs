@@ -2,6 +2,7 @@ using System.Text;
 using Amazon.S3.Model;
 using Ambry.Feed;
 using Ambry.Feed.Delivery;
+using Ambry.Feed.Failures;
 using Ambry.Feed.Replication;
 using Ambry.Feed.Targets;
 using Ambry.Integration.Tests.Support;
@@ -92,6 +93,27 @@ internal sealed class SteppedReplication(AmbryFixture here, AmbryFixture there) 
         {
             await item.SendAsync(isAhead: false, default);
         }
+    }
+
+    /// <summary>Stores how far the test has read in a key's shard, as a worker does once a second.</summary>
+    public async Task StoreReaderAsync(string key)
+    {
+        int shard = RouteOf(key).Shard;
+        FeedReader stored = await Feed.Readers.FindAsync(shard, Name, default) ?? new FeedReader(Name, default);
+        await Feed.Readers.TakeAsync(shard, stored with { Position = _read.Positions[shard] }, default);
+    }
+
+    public async Task<List<FailedItem>> SkipAllAsync()
+    {
+        List<FailedItem> all = [];
+        for (FailureCursor? next = new(Shard: 0); next is not null;)
+        {
+            (var items, next) = await FailedItems.Of(Services, _target.Definition, new(FailureAction.Skip, null, null))
+                .RunAsync(next, default);
+            all.AddRange(items);
+        }
+
+        return all;
     }
 
     /// <summary>Starts the real workers, with the readers that a worker of this release or of 0.3.0 has left.</summary>
