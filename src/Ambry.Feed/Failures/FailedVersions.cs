@@ -23,6 +23,8 @@ internal sealed class FailedVersions(FeedServices services, TargetDefinition tar
     /// <summary>The same for the gaps, which come last. The cursor's number then counts their rules.</summary>
     private const string GapsPlace = "~~";
 
+    private const string InBacklog = "it is still in the target's backlog; skip it again when that has gone";
+
     private readonly KnownTarget _known = target.ToKnown(services.GatewayOptions.OwnerId);
 
     /// <summary>An item covers a whole key, and fails at the oldest version that a destination lacks.</summary>
@@ -125,6 +127,13 @@ internal sealed class FailedVersions(FeedServices services, TargetDefinition tar
 
     private async Task<FailureCursor?> VisitLettersAsync(FailureCursor cursor, CancellationToken token)
     {
+        // A held deletion without a letter would outlast the skip. This comes first, since it may get one meanwhile.
+        if (Query.Action == FailureAction.Skip && cursor.Key == "" && _known.HoldsDeletions
+            && await OpenDeletions.FindWaitingAsync(Services, Target, Query.Matches, token) is var (bucket, waiting))
+        {
+            Add(new(bucket, waiting.Key, waiting.VersionId, ItemState.SetAside, InBacklog));
+        }
+
         var letters = new DeadLetters(Services, Target);
         var (names, isTruncated) = await letters.ListAsync(cursor.Key, PageItems, token);
         foreach (string name in names)
@@ -139,7 +148,7 @@ internal sealed class FailedVersions(FeedServices services, TargetDefinition tar
                         : (ItemState.Delivered, letter.Reason),
                     FailureAction.Skip when change.Kind == VersionChangeKind.Deletion
                         && await Workers.MayRepeatAsync(change.Shard, change.Sequence, token) =>
-                        (ItemState.SetAside, "it is still in the target's backlog; skip it again when that has gone"),
+                        (ItemState.SetAside, InBacklog),
                     FailureAction.Skip => (ItemState.Skipped, letter.Reason),
                     _ => (ItemState.SetAside, letter.Reason),
                 };

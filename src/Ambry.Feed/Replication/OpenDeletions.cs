@@ -1,6 +1,7 @@
 using System.Runtime.CompilerServices;
 using Ambry.Feed.Delivery;
 using Ambry.Feed.Notifications;
+using Ambry.Feed.Targets;
 using Ambry.Gateway.Replication;
 using Ambry.Metadata.Feed;
 
@@ -33,12 +34,9 @@ internal static class OpenDeletions
             var missed = new MissedChanges(services, target);
             await foreach (FeedRecord record in ListBacklogAsync(services.Feed, target.Name, missed, token))
             {
-                if (record.Bucket == source.Bucket.Id && record.IsOfVersion
-                    && VersionChange.Of(record) is { Kind: VersionChangeKind.Deletion } change
-                    && source.Rules.Select(record.Key, [])
-                        .FirstOrDefault(one => one.Target == target.Name && change.Concerns(one)) is { } rule)
+                if (record.Bucket == source.Bucket.Id && Of(record, source, target.Name) is { } open)
                 {
-                    yield return new(rule, change.Key, change.Version.Id, record.Time, Failure: null);
+                    yield return open;
                 }
             }
 
@@ -59,6 +57,31 @@ internal static class OpenDeletions
             }
         }
     }
+
+    /// <summary>Returns the first deletion in a target's backlog whose bucket and key match.</summary>
+    public static async Task<(string Bucket, OpenDeletion Deletion)?> FindWaitingAsync(
+        FeedServices services, TargetDefinition target, Func<string, string, bool> matches, CancellationToken token)
+    {
+        ChangeFeed feed = services.Feed;
+        await foreach (var record in ListBacklogAsync(feed, target.Name, new MissedChanges(services, target), token))
+        {
+            if (record.Kind == RecordKind.Removed
+                && await ReplicatedBucket.FindAsync(services.Metadata, feed.FindBucket(record.Bucket), token) is { } of
+                && Of(record, of, target.Name) is { } open && matches(of.Bucket.Name, open.Key))
+            {
+                return (of.Bucket.Name, open);
+            }
+        }
+
+        return null;
+    }
+
+    private static OpenDeletion? Of(FeedRecord record, ReplicatedBucket source, string target) =>
+        record.IsOfVersion && VersionChange.Of(record) is { Kind: VersionChangeKind.Deletion } change
+        && source.Rules.Select(record.Key, [])
+            .FirstOrDefault(one => one.Target == target && change.Concerns(one)) is { } rule
+            ? new(rule, change.Key, change.Version.Id, record.Time, Failure: null)
+            : null;
 
     private static async IAsyncEnumerable<FeedRecord> ListBacklogAsync(
         ChangeFeed feed, string target, MissedChanges missed, [EnumeratorCancellation] CancellationToken token)

@@ -160,6 +160,19 @@ public sealed class ReplicatedDeletionTests(FeedStores stores) : IAsyncLifetime,
     }
 
     [Fact]
+    public async Task A_skip_names_a_held_deletion_that_has_no_letter_yet()
+    {
+        string id = await _pair.PutAsync("a", "1");
+        await SendAsync("a");
+        await _pair.StoreReaderAsync("a");
+        await _pair.DeleteAsync("a", id);
+
+        FailedItem left = (await _pair.SkipAllAsync(holdsDeletions: true)).ShouldHaveSingleItem();
+
+        (left.VersionId, left.State).ShouldBe((id, ItemState.SetAside));
+    }
+
+    [Fact]
     public async Task Dropped_deletions_fail_the_status_until_an_operator_skips_them()
     {
         // Other tests read the first store's feed from its start.

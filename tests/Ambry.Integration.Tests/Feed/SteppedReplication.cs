@@ -103,13 +103,14 @@ internal sealed class SteppedReplication(AmbryFixture here, AmbryFixture there) 
         await Feed.Readers.TakeAsync(shard, stored with { Position = _read.Positions[shard] }, default);
     }
 
-    public async Task<List<FailedItem>> SkipAllAsync()
+    public async Task<List<FailedItem>> SkipAllAsync(bool holdsDeletions = false)
     {
+        var target = _target.Definition with { Minio = holdsDeletions ? new() { HoldsDeletions = true } : null };
         List<FailedItem> all = [];
         for (FailureCursor? next = new(Shard: 0); next is not null;)
         {
-            (var items, next) = await FailedItems.Of(Services, _target.Definition, new(FailureAction.Skip, null, null))
-                .RunAsync(next, default);
+            (var items, next) =
+                await FailedItems.Of(Services, target, new(FailureAction.Skip, null, null)).RunAsync(next, default);
             all.AddRange(items);
         }
 
